@@ -99,9 +99,10 @@ async function expiresWithin(stage: Stage, timeoutMs: number, waitMs: number): P
   const [owner, witness] = [stage.create(0, timeoutMs), await stage.open()];
   const path = await owner.zk.create('/owner-', '', CONTENDER);
   owner.stall();
+  const waited = pause(waitMs, false, { ref: false });
   const { promise: deleted, resolve } = Promise.withResolvers<boolean>();
   assert.ok(await witness.exists(path, () => resolve(true)));
-  return Promise.race([deleted, pause(waitMs, false, { ref: false })]);
+  return Promise.race([deleted, waited]);
 }
 
 export const BUGGY_CLIENTS: readonly BuggyClient[] = [
@@ -161,12 +162,11 @@ export const BUGGY_CLIENTS: readonly BuggyClient[] = [
     bug: 'restarts, waits for its timeout and 0.5 s, and registers once',
     onApache: 'sometimes',
     async shows(stage) {
-      // An expiry is rounded up to the next tick, so these start at different moments of one.
-      const attempts = [0, 700, 1_400].map(async (startMs) => {
-        await pause(startMs);
-        return expiresWithin(stage, 4_000, 4_500);
-      });
-      return (await Promise.all(attempts)).includes(false);
+      // An expiry is rounded up to the next tick. A lucky attempt thus ends on a tick, and the next one starts at
+      // the worst moment, just after it.
+      for (let round = 0; round < 5; round++)
+        if (!(await expiresWithin(stage, 4_000, 4_500))) return true;
+      return false;
     },
   },
   {
