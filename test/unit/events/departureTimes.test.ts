@@ -47,6 +47,19 @@ test('a reopened tab that closes at once is not dated with its predecessor', () 
   ).toEqual([1_000, 3_000]);
 });
 
+test('the tab of a stopped server is not dated by a link that has come up since', () => {
+  const seat = { kind: 'participant', disk: 'here', presence: 'here', state: null };
+  expect(
+    dateDepartures({
+      1_000: link('down'),
+      1_001: { type: 'seat', seat },
+      1_005: link('up'),
+      3_000: link('down'),
+      3_010: presence('closed', 'a'),
+    }),
+  ).toEqual([3_000]);
+});
+
 const broken = { topic: 'connection', type: 'closed', port: 'quorum', by: 'them', reason: '' };
 const crash = (server: number) => ({
   type: 'deed',

@@ -83,8 +83,16 @@ const byTime = (one: Entry, other: Entry): number =>
 const isReport = ({ record: { event } }: Entry): boolean =>
   event.type === 'presence' || event.type === 'seat';
 
-const hasLeft = (reports: readonly Entry[] = []): boolean =>
+const hasLeft = (reports: readonly Entry[]): boolean =>
   reports.some(({ record }) => isDeparture(record.event));
+
+/** Unlike `hasLeft`, this is false for a server that has stopped in a tab that is still open. */
+const hasTabLeft = (reports: readonly Entry[] = []): boolean =>
+  reports.some(
+    ({ record: { event } }) =>
+      readDeparture(event) !== null ||
+      (event.type === 'seat' && event.seat?.departure !== undefined),
+  );
 
 const isOtherTabsDeparture = ({ record: { event } }: Entry, tab: string | undefined): boolean =>
   event.type === 'presence' && isDeparture(event) && (event.tab ?? tab) !== (tab ?? event.tab);
@@ -154,7 +162,11 @@ export function backdateDepartures(
       breaks.set(lost, { atMs: entry.clockMs, reports: [] });
     }
     // The link is up again, so the earlier break was not caused by a departure.
-    if (event.type === 'link' && event.state === 'up' && !hasLeft(breaks.get(event.peer)?.reports))
+    if (
+      event.type === 'link' &&
+      event.state === 'up' &&
+      !hasTabLeft(breaks.get(event.peer)?.reports)
+    )
       breaks.delete(event.peer);
     if (event.type !== 'presence' && event.type !== 'seat') continue;
     const first = breaks.get(event.peer);
