@@ -95,7 +95,11 @@ export function describeJoin(
 ): EventGroup | null {
   const end = findLast(entries, 'upToDate');
   if (end === undefined) return null;
-  const chosen = findLast(entries, 'syncChosen');
+  // If this tab has missed the end of the server's previous join, `entries` has that join's choice too.
+  const chosen = findLast(
+    entries.filter(({ atMs }) => atMs >= fromMs),
+    'syncChosen',
+  );
   const sync = chosen?.record.event.type === 'syncChosen' ? chosen.record.event : null;
   const leader = Number(leaderIn(end));
   return {
