@@ -164,6 +164,17 @@ export class ElectionChecker {
       ...history.list('proposed').filter(({ paths = [], errorCode }) => paths[0] ?? errorCode),
       ...history.list('state').filter(({ cause }) => cause.kind === 'started'),
     ].some(({ atMs }) => atMs > start.atMs - MAX_AGE_MS / 4);
+    // A page cannot know what a voter does that it does not hear, so it then drops the announcement.
+    const hasLostContact = page.timeline.explained.some(
+      ({ atMs, record: { sid, event } }) =>
+        event.type === 'presence' &&
+        event.state === 'silent' &&
+        Number(sid) === viewer &&
+        picture.membership.isVoter(event.peer) &&
+        Number(event.peer) !== picture.facts.of(start.sid).election?.previousLeader &&
+        atMs - page.tab.clock.originMs > start.atMs,
+    );
+    if (hasLostContact) return;
     // The other topics are about this tab's own trouble.
     const isAboutLeader = ['leading', 'missing', 'news'].includes(caption.topic);
     if (hasHeard && isAboutLeader && !hasLaterNews && !this.#announced.get(page)?.has(start.epoch))

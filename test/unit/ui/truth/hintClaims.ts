@@ -15,8 +15,13 @@ export function* checkHint({ hint }: Screen, room: WatchedRoom, viewer: number) 
   const said = `${hint.title}. ${hint.text}`;
   const leader = room.leader?.sid;
   const serves = (sid: number) => room.peer(sid)?.status().serving === true;
+  // A room cuts a server's power by freezing it too, but that process cannot resume.
+  const hasLostPower = (sid: number) =>
+    room.history.faults.findLast(
+      ({ line, isApplied }) => isApplied && [`freeze ${sid}`, `powerOff ${sid}`].includes(line),
+    )?.line === `powerOff ${sid}`;
   const isFrozen = (sid: number) =>
-    room.pages.get(sid)?.tab.server.host.condition.isFrozen === true;
+    room.pages.get(sid)?.tab.server.host.condition.isFrozen === true && !hasLostPower(sid);
   const claims: [RegExp, (sid: number) => boolean][] = [
     [/needs a quorum/, () => !serves(viewer)],
     [/^Bring server (\d+) back/, (sid) => !serves(sid)],

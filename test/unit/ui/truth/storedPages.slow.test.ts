@@ -25,3 +25,27 @@ test('advice that a quick user has already followed was true a moment ago', () =
     ['close', 2],
     ['fault', 1, 'start 3'],
   ]));
+
+test('the guide says that a server without power is not running', () =>
+  replay(
+    {
+      seed: 731902557,
+      voterCount: 3,
+      tabCount: 5,
+      guests: [2],
+      linkDelayMs: 0,
+      skewMs: -3000,
+      isSlow: false,
+      Page: StatePage,
+    },
+    [
+      ['stall', 3, { afterMs: 36, durationMs: 6000 }],
+      ['check'],
+      ['startCatchUp', 2, 'DIFF'],
+      ['finishCatchUp'],
+      ['check'],
+      ['fault', 1, 'powerOff 1'],
+      ['write', 2, 'w0'],
+      ['check'],
+    ],
+  ));
