@@ -160,6 +160,12 @@ export class BusyTree {
     return tree;
   }
 
+  /** Call before every write, since it may replace a value or an ACL. */
+  #noteAcls(tree: Tree): void {
+    for (const { data, acl } of tree.values())
+      this.#aclsOfValue.set(data, new Set(this.#aclsOfValue.get(data)).add(acl));
+  }
+
   /** Perhaps writes at or below `root`. */
   async disturb(root: string, weight: number): Promise<void> {
     const [random, other] = [this.#random, this.#other];
@@ -174,7 +180,9 @@ export class BusyTree {
       create: () => other.create(path, random.chance(0.5) ? null : this.drawValue(), { mode }),
     };
     const kinds = ['set', 'acl', 'acl', 'delete', 'recreate'] as const;
-    const kind = this.look().has(path) ? random.pick(kinds) : 'create';
+    const before = this.look();
+    this.#noteAcls(before);
+    const kind = before.has(path) ? random.pick(kinds) : 'create';
     try {
       await writes[kind]();
       this.theirs.push({ path, kind });
@@ -214,8 +222,7 @@ export class BusyTree {
       const before = this.look();
       const [outcome] = await Promise.allSettled([send()]);
       const after = this.look();
-      for (const { data, acl } of before.values())
-        this.#aclsOfValue.set(data, new Set(this.#aclsOfValue.get(data)).add(acl));
+      this.#noteAcls(before);
       for (const at of new Set([...before.keys(), ...after.keys()])) {
         const since = theirs.slice(readAt.get(at) ?? start).filter((write) => write.path === at);
         const isBlind = since.some(
