@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'vitest';
 import type { ProbeRecord } from '../../../../src/core/ports/probe.ts';
+import { OpCode } from '../../../../src/core/wire/opCodes.ts';
 import {
   formatFilmHeader,
   formatFilmRecord,
@@ -63,7 +64,16 @@ function countAsPages(record: TestRecord) {
     return { unrecordedCount, changeCount: changes.length };
   };
   const sample = keepTxns((zxid) => zxid % 3n === 0n)(record.records);
-  return { whole: count(record.records), sampled: count(sample), txnCount: txns.length };
+  // The events name only the znodes that a multi changes, so one that only checks is unrecorded.
+  const checkOnlyCount = txns.filter(
+    ({ txnType, paths, refused }) => txnType === OpCode.multi && paths.length === 0 && !refused,
+  ).length;
+  return {
+    whole: count(record.records),
+    sampled: count(sample),
+    txnCount: txns.length,
+    checkOnlyCount,
+  };
 }
 
 test.concurrent.for(seeds)('the history of seed %d can have happened', async (seed, { expect }) => {
@@ -109,8 +119,8 @@ test.concurrent.for(seeds)('the history of seed %d can have happened', async (se
     expect(wrong, `With ${name}: ${text}`).toEqual([]);
   }
 
-  const { whole, sampled, txnCount } = countAsPages(record);
-  expect(whole.unrecordedCount).toBe(0);
+  const { whole, sampled, txnCount, checkOnlyCount } = countAsPages(record);
+  expect(whole.unrecordedCount).toBe(checkOnlyCount);
   expect(sampled.unrecordedCount).toBeGreaterThan(0);
   expect(sampled.changeCount + sampled.unrecordedCount).toBeGreaterThanOrEqual(whole.changeCount);
   expect(sampled.changeCount + sampled.unrecordedCount).toBeLessThanOrEqual(txnCount);
