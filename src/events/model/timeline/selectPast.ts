@@ -22,6 +22,8 @@ const CHECKS_MS = 30_000;
 const LOG_STEP_TXN_COUNT = 10;
 /** Three rounds of pings, which shows both the last ping and whether pings were being recorded. */
 const PINGS_MS = 3_500;
+/** A room's leader pings once a second, so a link without a packet for this long is silent. */
+const SILENCE_MS = 2_000;
 const SLICE_ENTRY_COUNT = 2_000;
 
 export interface Selection {
@@ -30,7 +32,7 @@ export interface Selection {
   readonly thinnedUntilMs: number;
 }
 
-/** @param hasPings keeps the pings around each fault, from which a learner's countdown starts */
+/** @param hasPings keeps the pings around each fault, and the last packet before a silence, from which a learner's countdown starts */
 export function* selectPast(timeline: Timeline, hasPings = false): Sliced<Selection> {
   const { commits } = timeline;
   const silences = hasPings ? yield* filterInSlices([...timeline.entries], mayStartSilence) : [];
@@ -62,6 +64,12 @@ export function* selectPast(timeline: Timeline, hasPings = false): Sliced<Select
       return isLast;
     }),
   );
+  const precedesSilence = trackSilences();
+  const lastPackets = yield* filterInSlices(
+    hasPings ? entries.toReversed() : [],
+    (entry) => precedesSilence(entry) && isNearSilence(entry),
+  );
+  const lastMessages = new Set(lastPackets.map((entry) => entry.row ?? entry));
   const isNeededForRow = trackListedEvents();
   const selected = yield* filterInSlices(entries, (entry) => {
     const { atMs, record } = entry;
@@ -71,6 +79,7 @@ export function* selectPast(timeline: Timeline, hasPings = false): Sliced<Select
     }
     if (record.event.topic === 'packet' && isHeartbeat(record.event)) return true;
     if (!isOfWrite(entry) || atMs >= thinnedUntilMs) return true;
+    if (lastMessages.has(entry.row ?? entry)) return true;
     return atMs >= listedFromMs && (isNeededForRow(entry) || logEnds.has(entry));
   });
   return { entries: selected, thinnedUntilMs };
@@ -95,6 +104,18 @@ const isOfWrite = ({ record: { event } }: Entry): boolean =>
 
 const mayStartSilence = ({ record: { event } }: Entry): boolean =>
   isRoomFault(event) || (event.type === 'presence' && event.state === 'silent');
+
+/** Returns a filter, for the newest entries first, that accepts a received packet after which its link was silent. */
+function trackSilences(): (entry: Entry) => boolean {
+  const nextMs = new Map<string, number>();
+  return ({ atMs, record: { sid, event } }) => {
+    if (event.topic !== 'packet' || event.type !== 'received') return false;
+    const link = `${event.peer} ${sid}`;
+    const isLast = (nextMs.get(link) ?? Infinity) - atMs > SILENCE_MS;
+    nextMs.set(link, atMs);
+    return isLast;
+  };
+}
 
 /**
  * Returns a filter that accepts a `seat` event only if the seat's role or status changed. Most `seat` events change

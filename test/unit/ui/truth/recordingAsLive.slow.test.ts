@@ -79,7 +79,12 @@ async function play(seed: number) {
   return { page, moments, isCut: fault === cut };
 }
 
-const SEEDS = Array.from({ length: sampleSize(6, 60) }, (_, at) => TEST_SEED + at);
+/** The leader freezes between a write and its next ping, and the recording has thinned that write. */
+const FROZEN_AFTER_WRITE = 731902484;
+const SEEDS = [
+  FROZEN_AFTER_WRITE,
+  ...Array.from({ length: sampleSize(6, 60) }, (_, at) => TEST_SEED + at),
+];
 
 test.each(SEEDS)('a leader that is cut off or silent (seed %i)', async (seed) => {
   const { page, moments, isCut } = await play(seed);
