@@ -164,7 +164,7 @@ export class ElectionChecker {
       ...history.list('proposed').filter(({ paths = [], errorCode }) => paths[0] ?? errorCode),
       ...history.list('state').filter(({ cause }) => cause.kind === 'started'),
     ].some(({ atMs }) => atMs > start.atMs - MAX_AGE_MS / 4);
-    // A page cannot know what a voter does that it does not hear, so it then drops the announcement.
+    // A page that loses contact with a voter drops the announcement, since it may be out of date.
     const hasLostContact = page.timeline.explained.some(
       ({ atMs, record: { sid, event } }) =>
         event.type === 'presence' &&
